@@ -17,6 +17,8 @@ int bench_transfers(const struct bench_options *options);
 int bench_rush(const struct bench_options *options);
 int bench_probe(const struct bench_options *options);
 int bench_year(const struct bench_options *options);
+int bench_nats(const struct bench_options *options);
+int bench_valkey(const struct bench_options *options);
 
 /* Prints "kezek-bench: " and the formatted message to standard error. Always returns 1, so that a
  * caller can write `return bench_fail(…)`. */

@@ -28,6 +28,7 @@ from collections.abc import Callable, Iterator
 
 import etcd
 import nodes
+import systems
 
 import country
 import network
@@ -129,7 +130,7 @@ class Etcd:
     def __init__(self, options: argparse.Namespace, count: int, directory: pathlib.Path, leads_first: bool) -> None:
         self.cities, self.leads_first = options.cities, leads_first
         prefixes = [["nsenter", "--target", str(holder.pid), "--net"] for holder in self.cities.holders]
-        self.etcd = etcd.Etcd(options.tools / "root", directory, self.cities.hosts[:count], prefixes)
+        self.etcd = etcd.Etcd(options.tools, directory, self.cities.hosts[:count], prefixes)
 
     def __enter__(self) -> "Etcd":
         self.etcd.__enter__()
@@ -282,7 +283,7 @@ def main() -> int:
     parser.add_argument("measures", nargs="*", choices=[*MEASURES, []], metavar="MEASURE",
                         help="Measurement to run, from the list above (default: all).")
     options = parser.parse_args()
-    etcd.fetch_tools(options.tools)  # The namespace has no route to the package server.
+    options.tools = systems.fetch_peers(options.tools)  # The namespace has no route to the package server.
     network.enter()
     try:
         with country.Country(COUNTRIES[-1]) as options.cities:

@@ -1,86 +1,71 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Debian's etcd beside Kezek: fetched without being installed, three nodes on loopback, puts by h2load.
+"""etcd as a peer for comparison: three members, driven by h2load.
 
-h2load speaks gRPC's bytes over HTTP/2: each request is one KV/Put of a 128-byte value under one key. That every put
-was done is seen from the revision, which grows by one with each.
+h2load repeats one gRPC request over HTTP/2. It does not read gRPC's status, so the puts are counted afterwards, by the
+version of their first key.
 """
 from __future__ import annotations
 
 import base64
+import dataclasses
 import json
-import os
 import pathlib
-import re
-import shutil
 import struct
 import subprocess
 import urllib.request
 from collections.abc import Sequence
+from typing import Any
 
 from nodes import cluster
-from peer_tls import Certificate
-from postgresql import Result, unpack
+from systems import GO_ENVIRONMENT, WARM_UP_S, Result, Shape, System, check_stored, run, summarize
 
-PACKAGES = "etcd-server|nghttp2-client|libnghttp2-14|libev4(t64)?|libjemalloc2|libjansson4|libxml2|libicu72"
 KEY, VALUE = b"application", b"v" * 128
-HANDSHAKE_MS = 20  # h2load's warm-up includes the handshakes, so each one extends it.
+OPTIONS = ["--quota-backend-bytes", 8 << 30, "--max-txn-ops", 4096, "--log-level", "error"]
 
 
-def fetch_tools(directory: pathlib.Path) -> pathlib.Path:
-    return unpack(directory / "root", PACKAGES)
+def encode_field(number: int, content: bytes) -> bytes:
+    """Returns a length-delimited field of Protocol Buffers, with less than 16 KiB of content."""
+    size = len(content)
+    return bytes([number << 3 | 2, *([size] if size < 128 else [size & 127 | 128, size >> 7])]) + content
 
 
-def put_message() -> bytes:
-    """An etcdserverpb.PutRequest as a gRPC message."""
-    request = b"\x0a" + bytes([len(KEY)]) + KEY + b"\x12" + struct.pack("<H", len(VALUE) & 0x7F | 0x80 | len(VALUE) >> 7 << 8) + VALUE
-    return b"\x00" + struct.pack(">I", len(request)) + request
+def encode_request(put_count: int) -> tuple[str, bytes]:
+    """Returns the method and the gRPC message for one put, or for a transaction with puts of different keys."""
+    keys = [KEY, *(b"%s%d" % (KEY, number) for number in range(1, put_count))]
+    puts = [encode_field(1, key) + encode_field(2, VALUE) for key in keys]
+    transaction = b"".join(encode_field(2, encode_field(2, put)) for put in puts)  # success { request_put }
+    method, message = ("Put", puts[0]) if put_count == 1 else ("Txn", transaction)
+    return method, struct.pack(">BI", 0, len(message)) + message
 
 
-class Etcd:
-    """A node for each of HOSTS. PREFIXES are put before their commands: another network namespace, say."""
-
+class Etcd(System):
     def __init__(self, tools: pathlib.Path, directory: pathlib.Path, hosts: Sequence[str] = ("127.0.0.1",) * 3,
-                 prefixes: Sequence[list[str]] = ([],) * 3, tls: Certificate | None = None):
-        self.tools, self.directory, self.prefixes = tools, directory, prefixes
-        self.tls, self.scheme = tls, "https" if tls else "http"
-        places = [f"{host}:{port}" for host, port in zip([*hosts, *hosts], cluster.free_ports(2 * len(hosts)))]
-        self.clients, self.peers = places[:len(hosts)], places[len(hosts):]
-        self.processes: list[subprocess.Popen] = []
+                 prefixes: Sequence[Sequence[str]] = ((),) * 3) -> None:
+        """There is a member on each of `hosts`. `prefixes` precede their commands, to enter a network namespace."""
+        super().__init__(tools, directory)
+        self.hosts, self.prefixes = hosts, prefixes
+        self.processes: list[subprocess.Popen[bytes]] = []
 
-    def __enter__(self) -> "Etcd":
-        self.directory.mkdir(parents=True)
-        (self.directory / "put").write_bytes(put_message())
-        roster = ",".join(f"n{i}={self.scheme}://{peer}" for i, peer in enumerate(self.peers))
-        tls = self.tls
-        files = [f"--cert-file={tls.path}", f"--key-file={tls.key}", f"--peer-cert-file={tls.path}",
-                 f"--peer-key-file={tls.key}", f"--peer-trusted-ca-file={tls.path}"] if tls else []
-        for i, (client, peer) in enumerate(zip(self.clients, self.peers)):
-            client_url, peer_url = f"{self.scheme}://{client}", f"{self.scheme}://{peer}"
-            with (self.directory / f"n{i}.log").open("wb") as log:
-                self.processes.append(subprocess.Popen(
-                    [*self.prefixes[i], str(self.tools / "usr/bin/etcd"), "--name", f"n{i}", "--data-dir", str(self.directory / f"n{i}"),
-                     "--listen-client-urls", client_url, "--advertise-client-urls", client_url,
-                     "--listen-peer-urls", peer_url, "--initial-advertise-peer-urls", peer_url,
-                     "--initial-cluster", roster, "--quota-backend-bytes", str(8 << 30), *files], stdout=log, stderr=log))
+    def start(self) -> None:
+        directory, count = self.make_directory(), len(self.hosts)
+        addresses = [f"{host}:{port}" for host, port in zip([*self.hosts] * 2, cluster.free_ports(2 * count))]
+        self.clients, peers = addresses[:count], [f"http://{address}" for address in addresses[count:]]
+        members = ",".join(f"n{number}={peer}" for number, peer in enumerate(peers))
+        self.processes = [
+            self.spawn([*prefix, self.tools / "usr/bin/etcd", "--name", f"n{number}", "--initial-cluster", members,
+                        "--listen-client-urls", f"http://{client}", "--advertise-client-urls", f"http://{client}",
+                        "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, *OPTIONS],
+                       directory / f"n{number}.log", cwd=directory, env=GO_ENVIRONMENT)
+            for number, (prefix, client, peer) in enumerate(zip(self.prefixes, self.clients, peers))]
         self.leader = cluster.wait_for(self.find_leader, 30, "etcd's leader")
-        if tls:
-            for address in self.clients + self.peers:
-                tls.connect(int(address.rpartition(":")[2])).close()
-        return self
+        self.version = self.post(self.leader, "/v3/maintenance/status", {})["version"]
 
-    def __exit__(self, *_):
-        for process in self.processes:
-            process.kill()
-            process.wait()
-        shutil.rmtree(self.directory)
-
-    def post(self, client: str, path: str, body: dict) -> dict:
-        request = urllib.request.Request(f"{self.scheme}://{client}{path}", json.dumps(body).encode())
-        with urllib.request.urlopen(request, timeout=5, context=self.tls and self.tls.context) as answer:
-            return json.load(answer)
+    def post(self, client: str, path: str, body: dict[str, Any]) -> Any:
+        with urllib.request.urlopen(f"http://{client}{path}", json.dumps(body).encode(), timeout=10) as response:
+            return json.load(response)
 
     def find_leader(self) -> str | None:
-        """The leader's address for clients."""
+        """Returns the leader's address for clients, or None unless a member that responds is the leader."""
         for client in self.clients:
             try:
                 status = self.post(client, "/v3/maintenance/status", {})
@@ -90,27 +75,18 @@ class Etcd:
                 return client
         return None
 
-    def revision(self) -> int:
-        key = base64.b64encode(KEY).decode()
-        return int(self.post(self.leader, "/v3/kv/range", {"key": key})["header"]["revision"])
-
-    def run(self, clients: int, in_flight: int, seconds: int) -> Result:
-        """CLIENTS connections to the leader with IN_FLIGHT puts outstanding each."""
-        log = self.directory / "requests"
-        log.unlink(missing_ok=True)
-        before = self.revision()
-        environment = {**os.environ, "LD_LIBRARY_PATH": str(self.tools / "usr/lib/x86_64-linux-gnu")}
-        warm_up_ms = 1000 + (clients * HANDSHAKE_MS if self.tls else 0)
-        output = subprocess.run(
-            [str(self.tools / "usr/bin/h2load"), "-D", str(seconds), "--warm-up-time", f"{warm_up_ms}ms",
-             "-c", str(clients), "-m", str(in_flight), "-t", "1",
-             "-d", str(self.directory / "put"), "-H", "content-type: application/grpc", "-H", "te: trailers",
-             f"--log-file={log}", f"{self.scheme}://{self.leader}/etcdserverpb.KV/Put"],
-            env=environment, check=True, capture_output=True, text=True).stdout
-        if self.tls and not re.search(r"time for connect: +0us +0us ", output):  # It omits those of the warm-up.
-            raise RuntimeError(f"etcd's handshakes outlasted the warm-up; use fewer --clients:\n{output}")
-        done = int(re.search(r"(\d+) succeeded", output)[1])
-        elapsed = sorted(int(line.split("\t")[2]) for line in log.read_text().splitlines())
-        if done == 0 or self.revision() - before < done:
-            raise RuntimeError(f"etcd did not do all puts:\n{output}")
-        return Result(done / seconds, elapsed[len(elapsed) // 2] / 1000, elapsed[len(elapsed) * 99 // 100] / 1000)
+    def write(self, shape: Shape, seconds: int) -> Result:
+        """Sends all of a connection's writes in flight as one transaction. The rate counts puts."""
+        directory = self.make_directory()
+        method, message = encode_request(shape.in_flight)
+        (directory / "request").write_bytes(message)
+        run(self.tools / "usr/bin/h2load", "--duration", WARM_UP_S + seconds, "--clients", shape.connections,
+            "--data", "request", "--header", "content-type: application/grpc", "--header", "te: trailers",
+            "--log-file", "log", f"http://{self.leader}/etcdserverpb.KV/{method}", cwd=directory)
+        rows = [map(int, line.split()) for line in (directory / "log").read_text().splitlines()]
+        requests = [((start_us + latency_us) / 1e6, latency_us / 1000) for start_us, _, latency_us in rows]
+        found = self.post(self.leader, "/v3/kv/range", {"key": base64.b64encode(KEY).decode()}).get("kvs")
+        check_stored(int(found[0]["version"]) if found else 0, len(requests))
+        begun = min((end - latency_ms / 1000 for end, latency_ms in requests), default=0) + WARM_UP_S
+        result = summarize(requests, begun, begun + seconds)
+        return dataclasses.replace(result, per_second=result.per_second * shape.in_flight)

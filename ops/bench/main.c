@@ -38,6 +38,10 @@ static const struct benchmark benchmarks[] = {
      BENCH_TRANSFERS, bench_transfers},
     {"year", "Simulate a year of one queue with and without wishes, and compare the outcomes",
      BENCH_YEAR, bench_year},
+    {"nats", "Publish messages to the NATS stream \"bench\", for a comparison", BENCH_NATS,
+     bench_nats},
+    {"valkey", "Append to the Valkey list \"bench\" with WAITAOF, for a comparison", BENCH_VALKEY,
+     bench_valkey},
 };
 
 #define BENCHMARK_COUNT (sizeof benchmarks / sizeof benchmarks[0])
@@ -52,10 +56,11 @@ static void print_help(FILE *out)
         (void)fprintf(out, "%s: %s\n", benchmarks[i].name, benchmarks[i].help);
         bench_options_print(benchmarks[i].command, out);
     }
-    (void)fputs("\nThe loads append, mix, position and failover are closed loops: each connection "
-                "keeps\n--outstanding requests in flight. Only probe sends requests at a fixed "
-                "rate.\nThe last line of a benchmark's output is a JSON object with its results.\n",
-                out);
+    (void)fputs(
+        "\nThe loads append, mix, position, failover, nats and valkey are closed loops: each "
+        "connection\nkeeps --outstanding requests in flight. Only probe sends requests at a fixed "
+        "rate.\nThe last line of a benchmark's output is a JSON object with its results.\n",
+        out);
 }
 
 static int run(int argc, char **argv)

@@ -11,7 +11,7 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 sys.path.insert(0, str(ROOT / "tests" / "cluster"))
 
-import cluster  # noqa: E402  (the same helper that the tests use)
+import cluster as cluster  # noqa: E402  (the same helper that the tests use)
 
 
 RELEASE = ROOT / "build" / "release"

@@ -19,6 +19,9 @@ enum bench_command {
     BENCH_YEAR = 256,
     BENCH_MORNING = 512,
     BENCH_TRANSFERS = 1024,
+    BENCH_NATS = 2048,
+    BENCH_VALKEY = 4096,
+    BENCH_PEERS = BENCH_NATS | BENCH_VALKEY,
     BENCH_LOADS = BENCH_APPEND | BENCH_MIX | BENCH_POSITION | BENCH_FAILOVER,
 };
 
@@ -26,6 +29,7 @@ struct bench_options {
     const char *endpoints; /* The nodes' client addresses. */
     const char *admin;     /* The nodes' admin addresses, or NULL to report no node metrics. */
     const char *data;      /* A node's data directory. */
+    uint64_t port;         /* The port of a compared system, on loopback. */
     uint64_t connections;
     uint64_t outstanding; /* The number of requests in flight on each connection. */
     uint64_t seconds;     /* The duration of the measurement, not including the warm-up. */
@@ -44,7 +48,8 @@ struct bench_options {
     uint64_t kindergartens;
     uint64_t movers;
     uint64_t linearizable;
-    uint64_t rate; /* The number of commands and queries per second that `probe` sends. */
+    uint64_t wait_first; /* Whether `valkey` sends WAIT before WAITAOF. */
+    uint64_t rate;       /* The number of commands and queries per second that `probe` sends. */
     uint64_t threads;
     uint64_t waiting;
     uint64_t entries;

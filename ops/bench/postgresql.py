@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Debian's PostgreSQL as a peer for comparison: a primary and two standbys on loopback, driven by pgbench.
+"""PostgreSQL as a peer for comparison: a primary and two standbys on loopback, driven by pgbench.
 
 As in Kezek, a write is acknowledged when two of the three servers have synced it. The remaining differences favour
 PostgreSQL: it does not look for a repeated request or child, and keeps no signed history. Its position query counts
@@ -7,7 +7,6 @@ one category after the other, where Kezek's also interleaves them.
 """
 from __future__ import annotations
 
-import contextlib
 import dataclasses
 import os
 import pathlib
@@ -17,28 +16,22 @@ import secrets
 import shutil
 import signal
 import subprocess
-import sys
-import tempfile
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterable
 from typing import Any
 
-from peer_tls import Certificate
+from nodes import cluster
+from systems import TERRITORIES, Result, Shape, System, check_stored, run, stop, summarize
 
-sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "tests/cluster"))
-
-import cluster  # noqa: E402
-
-PACKAGES = "postgresql(-client)?-[0-9]+|libpq5|libicu[0-9]+"
 WARM_UP_S_MAX = 120
 SETTINGS = """
 listen_addresses = '127.0.0.1'
 unix_socket_directories = ''
 max_connections = 1100
 shared_buffers = 512MB
+min_wal_size = 1GB
 max_wal_size = 4GB
 wal_keep_size = 1GB
 jit = off
-ssl_min_protocol_version = 'TLSv1.3'
 synchronous_commit = on
 synchronous_standby_names = 'ANY 1 (*)'
 """
@@ -64,45 +57,6 @@ WHERE own.number = :number AND (ahead.category, ahead.number) <= (own.category, 
 """
 
 
-def find_programs(root: pathlib.Path) -> pathlib.Path | None:
-    """Returns the directory with the newest server's programs in a tree of installed or unpacked packages."""
-    found = [server.parent for server in root.glob("usr/lib/postgresql/*/bin/postgres")]
-    return max(found, key=lambda path: float(path.parent.name)) if found else None
-
-
-def unpack(root: pathlib.Path, pattern: str) -> pathlib.Path:
-    """Downloads the packages whose names match into a tree, once. Nothing is installed and no service starts."""
-    if not root.exists():
-        unfinished = root.with_suffix(".unfinished")
-        shutil.rmtree(unfinished, ignore_errors=True)
-        unfinished.mkdir(parents=True)
-        if subprocess.run(["apt-get", "download", "-qq", f"^({pattern})$"], cwd=unfinished).returncode != 0:
-            raise RuntimeError(f"apt cannot download {pattern}; run `apt-get update`")
-        for archive in list(unfinished.glob("*.deb")):
-            subprocess.run(["dpkg", "-x", archive, unfinished], check=True)
-            archive.unlink()
-        unfinished.rename(root)
-    return root
-
-
-@dataclasses.dataclass(frozen=True)
-class Result:
-    """What the clients of any of the compared systems saw in one run."""
-
-    per_second: float
-    p50_ms: float
-    p99_ms: float
-
-
-def summarize(transactions: list[tuple[float, float]], begun: float, ended: float) -> Result:
-    """Takes the end in seconds and the latency in milliseconds of each transaction, and counts those in a period."""
-    latencies = sorted(latency for end, latency in transactions if begun < end <= ended)
-    if not latencies:
-        raise RuntimeError("no request was completed after the warm-up; use a larger --seconds")
-    return Result(len(latencies) / (ended - begun), latencies[len(latencies) // 2],
-                  latencies[len(latencies) * 99 // 100])
-
-
 def await_period(reports: Iterable[str], clients: int, seconds: int) -> tuple[float, float]:
     """Reads pgbench's reports until it has run for `seconds` after the warm-up, and returns that period.
 
@@ -122,58 +76,57 @@ def await_period(reports: Iterable[str], clients: int, seconds: int) -> tuple[fl
     raise RuntimeError(f"pgbench exited before the end of the measurement:\n{output}")
 
 
-class PostgreSQL:
-    """Three servers, whose files are created once and serve every start."""
+class PostgreSQL(System):
+    """The servers' files are created once and serve every start, as in a database that has been running for a while."""
 
-    def __init__(self, root: pathlib.Path, certificate: Certificate, files: contextlib.ExitStack) -> None:
-        """`root` is / or a tree with PACKAGES. The servers' files are deleted when `files` is closed."""
-        self.directory = pathlib.Path(files.enter_context(tempfile.TemporaryDirectory(prefix="kezek-postgresql-")))
+    def __init__(self, tools: pathlib.Path, directory: pathlib.Path) -> None:
+        super().__init__(tools, directory)
         self.ports: list[int] = cluster.free_ports(3)
-        password = secrets.token_hex(16)
+        self.password = secrets.token_hex(16)
         environment = {"PATH": os.environ["PATH"], "PGHOST": "127.0.0.1", "PGPORT": str(self.ports[0]),
-                       "PGUSER": "postgres", "PGDATABASE": "postgres", "PGPASSWORD": password}
-        self.process_options: dict[str, Any] = {"cwd": self.directory, "env": environment}
-        if root != pathlib.Path("/"):  # The user nobody may be unable to reach the original.
-            root = shutil.copytree(root, self.directory / "root", symlinks=True)
-            environment["LD_LIBRARY_PATH"] = ":".join(map(str, root.glob("usr/lib/*-linux-*")))
-        if os.geteuid() == 0:  # The server refuses to run as root.
+                       "PGUSER": "postgres", "PGDATABASE": "postgres", "PGPASSWORD": self.password}
+        self.process_options: dict[str, Any] = {"cwd": directory, "env": environment}
+
+    def create(self) -> None:
+        if os.geteuid() == 0:  # The server refuses to run as root, and the user nobody may not reach the tools.
+            self.tools = shutil.copytree(self.tools, self.directory / "tools", symlinks=True)
             nobody = pwd.getpwnam("nobody")
             os.chown(self.directory, nobody.pw_uid, nobody.pw_gid)
             self.process_options |= {"user": nobody.pw_uid, "group": nobody.pw_gid, "extra_groups": []}
-        programs = find_programs(root)
-        assert programs is not None
-        self.programs = programs
-        self.run("initdb", "--pgdata=0", "--username=postgres", "--auth=md5", "--pwfile", self.write(password),
-                 "--no-locale", "--no-sync")
+        [self.programs] = self.tools.glob("usr/lib/postgresql/*/bin")
+        self.run("initdb", "--pgdata=0", "--username=postgres", "--auth=scram-sha-256", "--no-locale", "--no-sync",
+                 "--pwfile", self.write_input(self.password))
         with (self.directory / "0/postgresql.conf").open("a") as configuration:
             configuration.write(SETTINGS)
-        for file in certificate.path, certificate.key:  # They have the names that the server expects.
-            shutil.chown(shutil.copy(file, self.directory / "0"), self.directory.stat().st_uid)
 
-    @contextlib.contextmanager
-    def running(self, tls: bool) -> Iterator[None]:
-        """Runs the servers. With `tls`, they refuse clients and standbys that do not use TLS 1.3."""
-        kind = "hostssl" if tls else "hostnossl"
-        (self.directory / "0/pg_hba.conf").write_text(f"{kind} all,replication all 127.0.0.1/32 md5\n")
-        with contextlib.ExitStack() as standbys, contextlib.ExitStack() as primary:
-            self.start(0, primary, f"--ssl={tls}")
-            for standby in (1, 2):
-                if not (self.directory / str(standby)).exists():
-                    self.run("pg_basebackup", f"--pgdata={standby}", "--write-recovery-conf", "--checkpoint=fast",
-                             "--no-sync")
-                    os.sync()  # This is faster than a sync of each file.
-                self.start(standby, standbys)
-            cluster.wait_for(lambda: self.query("SELECT count(*) FROM pg_stat_replication "
-                                                "WHERE sync_state = 'quorum' AND state = 'streaming'") == "2",
-                             what="two synchronous standbys")
-            encrypted = int(self.query("SELECT count(*) FROM pg_stat_ssl WHERE version = 'TLSv1.3'"))
-            if encrypted < 3 if tls else encrypted:
-                raise RuntimeError(f"PostgreSQL with ssl={tls} uses TLS 1.3 for {encrypted} of its connections, which "
-                                   "are those of a client and two standbys")
-            yield
-            self.query("DROP TABLE IF EXISTS application")  # The shutdown then need not write the table.
+    def start(self) -> None:
+        if not (self.directory / "0").exists():
+            self.create()
+        primary = self.start_server(0)
+        for standby in (1, 2):
+            if not (self.directory / str(standby)).exists():
+                self.run("pg_basebackup", f"--pgdata={standby}", "--write-recovery-conf", "--checkpoint=fast",
+                         "--no-sync")
+                os.sync()  # This is faster than a sync of each file.
+            self.start_server(standby)
+        self.callback(stop, primary, signal.SIGINT)  # It stops first, so that the standbys receive its whole log.
+        cluster.wait_for(lambda: self.query("SELECT count(*) FROM pg_stat_replication "
+                                            "WHERE sync_state = 'quorum' AND state = 'streaming'") == "2",
+                         what="two synchronous standbys")
+        self.version = self.query("SHOW server_version").split()[0]
+        self.query(SCHEMA)
 
-    def write(self, text: str) -> pathlib.Path:
+    def start_server(self, number: int) -> subprocess.Popen[bytes]:
+        log = self.directory / f"{number}.log"
+        server = self.spawn([self.programs / "postgres", "-D", number, "-p", self.ports[number]], log,
+                            **self.process_options)
+        self.callback(stop, server, signal.SIGINT)  # A clean shutdown leaves nothing to recover.
+        cluster.wait_for(lambda: server.poll() is not None or "ready to accept" in log.read_text(), what="PostgreSQL")
+        if server.returncode is not None:
+            raise RuntimeError(f"PostgreSQL exited with {server.returncode}:\n{log.read_text()}")
+        return server
+
+    def write_input(self, text: str) -> pathlib.Path:
         """Returns a file with this text, which the servers' user can read."""
         path = self.directory / "input"
         path.write_text(text)
@@ -181,33 +134,19 @@ class PostgreSQL:
         return path
 
     def run(self, program: str, *words: object) -> str:
-        done = subprocess.run([self.programs / program, *map(str, words)], capture_output=True, text=True,
-                              **self.process_options)
-        if done.returncode != 0:
-            raise RuntimeError(f"{program} exited with {done.returncode}:\n{done.stdout}{done.stderr}")
-        return str(done.stdout)
+        return run(self.programs / program, *words, **self.process_options)
 
     def query(self, text: str) -> str:
-        return self.run("psql", "-qAtX", "-v", "ON_ERROR_STOP=1", "-f", self.write(text)).strip()
-
-    def start(self, number: int, stack: contextlib.ExitStack, *options: str) -> None:
-        log = self.directory / f"{number}.log"
-        with log.open("wb") as output:
-            server = subprocess.Popen([self.programs / "postgres", "-D", str(number), "-p", str(self.ports[number]),
-                                       *options], stdout=output, stderr=output, **self.process_options)
-        stack.callback(server.wait)
-        stack.callback(server.send_signal, signal.SIGINT)  # A clean shutdown leaves nothing to recover.
-        cluster.wait_for(lambda: server.poll() is not None or "ready to accept" in log.read_text(), what="PostgreSQL")
-        if server.returncode is not None:
-            raise RuntimeError(f"PostgreSQL exited with {server.returncode}:\n{log.read_text()}")
+        return self.run("psql", "-qAtX", "-v", "ON_ERROR_STOP=1", "-f", self.write_input(text)).strip()
 
     def drive(self, script: str, clients: int, seconds: int) -> tuple[Result, int]:
         """Runs a script on the primary as a prepared statement. Also returns the count of all its transactions."""
         command = [f"{self.programs}/pgbench", "--no-vacuum", "--protocol=prepared", f"--client={clients}",
-                   f"--jobs={min(clients, os.cpu_count() or 1)}", f"--file={self.write(script)}", "--log",
-                   "--progress=1", "--progress-timestamp", f"--time={WARM_UP_S_MAX + seconds}"]
+                   f"--jobs={min(clients, os.cpu_count() or 1)}", f"--file={self.write_input(script)}",
+                   "--log", "--progress=1", "--progress-timestamp", f"--time={WARM_UP_S_MAX + seconds}"]
         pgbench = subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                                    **self.process_options)
+        self.callback(stop, pgbench)
         period = await_period(pgbench.stdout or [], clients, seconds)
         pgbench.send_signal(signal.SIGALRM)  # This is how its own time limit ends a run.
         output = pgbench.communicate()[0]
@@ -221,20 +160,17 @@ class PostgreSQL:
             log.unlink()
         return summarize(transactions, *period), len(transactions)
 
-    def insert(self, clients: int, rows: int, seconds: int, territories: int) -> Result:
-        """Inserts applications into an empty table, `rows` in each transaction. The rate counts rows."""
-        self.query(SCHEMA)
+    def write(self, shape: Shape, seconds: int) -> Result:
+        """Inserts all of a connection's writes in flight with one statement. The rate counts rows."""
+        rows = shape.in_flight
         batch = f"FROM generate_series(1, {rows})" if rows > 1 else ""
-        result, count = self.drive(INSERT.replace(":territories", str(territories)) + batch, clients, seconds)
-        if int(self.query("SELECT count(*) FROM application")) < count * rows:
-            raise RuntimeError("PostgreSQL does not have all acknowledged applications")
+        result, count = self.drive(INSERT.replace(":territories", str(TERRITORIES)) + batch, shape.connections, seconds)
+        check_stored(int(self.query("SELECT count(*) FROM application")), count * rows)
+        self.query("DROP TABLE application")  # The shutdown then need not write the table.
         return dataclasses.replace(result, per_second=result.per_second * rows)
 
-    def fill(self, children: int) -> None:
-        """Leaves this many children in one territory. After VACUUM, a count reads nothing but the index."""
-        self.query(f"{SCHEMA} {INSERT.replace(':territories', '1')} FROM generate_series(1, {children});"
+    def position(self, shape: Shape, seconds: int, children: int) -> Result:
+        """After VACUUM, a count reads nothing but the index."""
+        self.query(f"{INSERT.replace(':territories', '1')} FROM generate_series(1, {children});"
                    "VACUUM (FREEZE, ANALYZE) application;")
-
-    def position(self, clients: int, seconds: int, children: int) -> Result:
-        """Queries the positions of random children, after fill()."""
-        return self.drive(POSITION.replace(":children", str(children)), clients, seconds)[0]
+        return self.drive(POSITION.replace(":children", str(children)), shape.connections, seconds)[0]
