@@ -60,6 +60,7 @@ function makeTown(children, { role = "clerk", byWishes = true, first } = {}) {
     const path = `applications/${one.application}`;
     answers[path] = one;
     accept(`${path}/wish`, (record) => (one.family.wishes = wishesIn(record)));
+    accept(`${path}/wish/twins`, (record, { twins }) => [record, ...twins.map(recordOf)].flatMap(wishesIn));
     accept(`${path}/twin`, (record) => (one.family.twins = [record.readUInt32LE(40)]));
     accept(`${path}/secret`, () => []);
     accept(`${path}/revoke`, (_, { wish }) => (wish ? wishesIn(recordOf(wish)) : []));
@@ -171,14 +172,25 @@ test("the desk and the work list name a place's language, and give a special que
   });
 });
 
-test("a list is written for both twins, and a failure after the first can be finished", async () => {
-  const { answers, written, refusals } = makeTown(twins());
-  refusals[`applications/${TWIN}/wish`] = refusal(429, "too_many");
+test("a list that ends a twin's break is written for both in one request", async () => {
+  const { answers, written } = makeTown(twins());
   await work(PATH, answers, async (page) => {
     await open(page, desk.wish);
     await add(page, "Айгөлек");
     await sees(page, `ends the break of this application: ${TWIN}`);
-    await page.locator(".coming[aria-busy=false]").waitFor(); // Like 0.6.0, this gateway takes one list at a time.
+    await submit(page);
+    await page.locator(".slip").waitFor();
+  });
+  assert.deepEqual(written, [[`${NUMBER}/wish/twins`, 3, 3]]);
+});
+
+test("a list is written for both waiting twins, and a failure after the first can be finished", async () => {
+  const { answers, written, refusals } = makeTown([child(NUMBER, { twins: [TWIN] }), child(TWIN, { twins: [NUMBER] })]);
+  refusals[`applications/${TWIN}/wish`] = refusal(429, "too_many");
+  await work(PATH, answers, async (page) => {
+    await open(page, desk.wish);
+    await add(page, "Айгөлек");
+    await page.locator(".coming[aria-busy=false]").waitFor();
     await submit(page);
     assert.match(await page.innerText("#unfinished dl"), new RegExp(`${NUMBER}\\s+Written[^]*${TWIN}\\s+Not written`));
     await button(page, step.finish).click();

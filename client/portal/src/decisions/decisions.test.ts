@@ -22,7 +22,7 @@ test("one entry is one decision, with all its effects", () => {
 });
 
 test("a higher category or an earlier date is not announced as adverse", () => {
-  const moves = [move("own_reclassified", 1, { category: "first_priority", by: -9 }), move("own_redated", 2, { by: -1 }), move("own_reclassified", 3, { category: "general" }), move("own_redated", 4, { by: 2 }), move("own_redated", 5)];
+  const moves = [move("own_reclassified", 1, { direction: "up" }), move("own_redated", 2, { direction: "up" }), move("own_reclassified", 3, { direction: "down" }), move("own_redated", 4, { direction: "down" }), move("own_redated", 5, { direction: "up" })];
   assert.deepEqual(selectRecent(findDecisions(history(...moves), [reason(5, "redate")]), DATE).map(({ index }) => index), [5, 4, 3]);
 });
 

@@ -87,7 +87,7 @@ export function Closing({ author, whole: first, section, onDone }: ClosingProps)
 }
 
 function Effects({ closure, kindergarten }: { closure: Closure; kindergarten: number }): JSX.Element {
-  const groups = GROUPS.flatMap((group) => (closure[group] ? { group, numbers: closure[group] } : []));
+  const groups = GROUPS.map((group) => ({ group, numbers: closure[group] }));
   const rows = groups.flatMap(({ group, numbers }) => numbers.map((application) => [application, words[group]]));
   const download = (): void => save(new Blob([sheetOf([[table.application, words.how], ...rows])], { type: "text/csv" }), `kezek-closure-${kindergarten}.csv`);
   return (
@@ -111,7 +111,6 @@ function Effects({ closure, kindergarten }: { closure: Closure; kindergarten: nu
           </li>
         ))}
       </ul>
-      {!closure.called && closure.free_places > 0 && <p class="note">{words.called_next}</p>}
       <p class="note">{words.notifies}</p>
       {rows.length > 0 && (
         <Way icon="save" onClick={download}>
