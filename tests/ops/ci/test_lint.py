@@ -25,6 +25,8 @@ PLANTED = {
     "tests/node_script": ("#!/usr/bin/env node\nmissing();\n", "no-undef"),
     "client/page.tsx": ("export const Page = (text: any) => <p>{text}</p>;\n", "no-explicit-any"),
     "ops/shell_script": ("#!/usr/bin/env bash\nrm $1\n", "SC2086"),
+    "statemachine/crooked.h": ("int  count;\n", "clang-format-violations"),
+    ".github/workflows/ci.yml": ("on: push\njobs:\n  test:\n    steps:\n      - run: ls\n", '"runs-on"'),
 }
 
 
@@ -45,7 +47,7 @@ class Lint(unittest.TestCase):
                               "add_library(planted log/product.c tests/source.c tests/clean.c)\n",
         }
         for path, content in files.items():
-            (cls.root / path).parent.mkdir(exist_ok=True)
+            (cls.root / path).parent.mkdir(parents=True, exist_ok=True)
             (cls.root / path).write_text(content)
         subprocess.run(["git", "init", "--quiet", cls.root], check=True)
 
