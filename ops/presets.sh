@@ -2,8 +2,6 @@
 # shellcheck shell=bash
 # Builds a CMake preset and runs its tests, for ops/try, ops/test and the stages of the long suite.
 
-cmake_options=()
-
 step() { printf '\n== %s (%d s so far)\n' "$*" $SECONDS; }
 
 # build PRESET [TARGET...]
@@ -14,7 +12,7 @@ build() {
     exec 8>"build/$1.lock"
     flock --nonblock 8 || { echo "Waiting for another build in build/$1." && flock 8; }
     echo "Building Kezek in build/$1. The log is build/$1.log."
-    ops/progress "Configuring build/$1" "build/$1.log" cmake --preset "$1" "${cmake_options[@]}"
+    ops/progress "Configuring build/$1" "build/$1.log" cmake --preset "$1"
     ops/progress "Building build/$1" "build/$1.log" cmake --build --preset "$1" --target "${targets[@]:-all}" -- -k 0
     exec 8>&-
 }

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Frames of peers to a driver. What decodes without entries is encoded to the same bytes again; and
  * whatever decodes is received by a live driver, node 3 of three, whose libraft must survive it
- * (build with KZ_RAFT_SOURCE to have its asserts).
+ * (the preset `fuzz` enables its assertions).
  *
  *   for each frame: u8 type, u8 peer (bits 0-1) and milliseconds to pass (bits 2-7), u16 size, body
  */
