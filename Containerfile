@@ -10,7 +10,7 @@ FROM ${MICROMAMBA} AS micromamba
 FROM ${BASE} AS compilers
 COPY ops/setup ops/packages.txt ops/debian-release ops/debian-mirror ops/private-apt.sh ops/progress ops/raft-source \
     ops/toolchain /opt/setup/ops/
-COPY ops/cmake/KezekRaft.cmake /opt/setup/ops/cmake/
+COPY ops/cmake/KezekHardening.cmake ops/cmake/KezekRaft.cmake /opt/setup/ops/cmake/
 COPY ops/cmake/libraft /opt/setup/ops/cmake/libraft
 # policy-rc.d keeps packages from starting their servers.
 RUN printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d && chmod +x /usr/sbin/policy-rc.d && \

@@ -59,7 +59,7 @@ struct kz_digest_value {
     uint8_t positions[KZ_HASH_SIZE];
 };
 
-enum kz_digest_outcome {
+enum [[nodiscard]] kz_digest_outcome {
     KZ_DIGEST_MATCH,
     KZ_DIGEST_MISMATCH, /* The local replay computed different values. */
     /* The digest cannot be checked, because the tracker has no state hash for the entry that it

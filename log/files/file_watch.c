@@ -46,13 +46,16 @@ struct kz_file_watch {
     struct open_file files[KZ_WATCHED_END];
     struct kz_identity identity;
     struct kz_vote vote;
-    char directory[];
+    size_t directory_size;
+    char directory[] __attribute__((counted_by(directory_size)));
 };
 
 struct kz_file_watch *kz_file_watch_create(const char *directory)
 {
-    struct kz_file_watch *watch = kz_alloc_zeroed(sizeof *watch + strlen(directory) + 1);
-    memcpy(watch->directory, directory, strlen(directory) + 1);
+    size_t size = strlen(directory) + 1;
+    struct kz_file_watch *watch = kz_alloc_zeroed(sizeof *watch + size);
+    watch->directory_size = size;
+    memcpy(watch->directory, directory, size);
     for (int file = 0; file < KZ_WATCHED_END; file++)
         watch->files[file].descriptor = -1;
     return watch;

@@ -208,7 +208,7 @@ struct leaf_list {
 struct kz_position_tree {
     struct kz_cached_tree queues;
     uint32_t count;
-    struct leaf_list lists[];
+    struct leaf_list lists[] __attribute__((counted_by(count)));
 };
 
 static enum kz_status read_list(void *data, unsigned level, uint64_t number,

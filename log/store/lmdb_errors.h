@@ -24,7 +24,8 @@ struct kz_store {
     bool has_reserve;
     MDB_txn *pinned; /* See pinned_read.h. Only `pinning_thread` uses this field. */
     const char *_Atomic pinning_thread;
-    char path[];
+    size_t path_size;
+    char path[] __attribute__((counted_by(path_size)));
 };
 
 /* Returns the status for CODE, which is an LMDB code or an errno. */

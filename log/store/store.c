@@ -276,8 +276,10 @@ static int open_with_map(struct kz_store *store, unsigned flags, uint64_t map_si
 
 static struct kz_store *allocate(const char *path)
 {
-    struct kz_store *store = kz_alloc_zeroed(sizeof *store + strlen(path) + 1);
-    memcpy(store->path, path, strlen(path) + 1);
+    size_t size = strlen(path) + 1;
+    struct kz_store *store = kz_alloc_zeroed(sizeof *store + size);
+    store->path_size = size;
+    memcpy(store->path, path, size);
     store->lock_file = -1;
     store->has_reserve = true;
     return store;

@@ -16,7 +16,9 @@ struct signature_job {
     struct kz_frame frame; /* The message. Its body is stored after `verdicts`. */
     STAILQ_ENTRY(signature_job) queue_entry;
     bool is_done;
-    uint8_t verdicts[]; /* The verification results: one enum kz_check for each command. */
+    uint32_t size; /* The size of the verdicts and the body together. */
+    /* The verification results: one enum kz_check for each command. */
+    uint8_t verdicts[] __attribute__((counted_by(size)));
 };
 
 static uint16_t count_of(const struct kz_frame *frame)
@@ -121,10 +123,10 @@ static void enqueue(struct kz_signature_pool *pool, const struct kz_event *event
 {
     const struct kz_frame *frame = &event->frame;
     struct signature_job *check = kz_alloc_resize(NULL, size_of(frame));
-    uint8_t *body = check->verdicts + count_of(frame);
 
-    *check = (struct signature_job){.link = event->link, .frame = *frame};
-    check->frame.body = memcpy(body, frame->body, frame->body_size);
+    *check = (struct signature_job){
+        .link = event->link, .frame = *frame, .size = size_of(frame) - sizeof *check};
+    check->frame.body = memcpy(check->verdicts + count_of(frame), frame->body, frame->body_size);
     pool->size += size_of(frame);
     *link_size_of(pool, event->link) += size_of(frame);
     STAILQ_INSERT_TAIL(&pool->pending, check, queue_entry);

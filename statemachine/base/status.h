@@ -5,7 +5,7 @@
 #ifndef KZ_BASE_STATUS_H
 #define KZ_BASE_STATUS_H
 
-enum kz_status {
+enum [[nodiscard]] kz_status {
     KZ_OK = 0,
     KZ_NO_MEMORY,   /* A memory allocation failed. */
     KZ_MALFORMED,   /* External input does not have the expected format. */

@@ -10,7 +10,7 @@
     "the state in memory is damaged: its records do not match its digest or indexes. It is not " \
     "saved, and a restart rebuilds it from the ledger. Test this machine's memory"
 
-enum kz_state_check { KZ_STATE_CHECKING, KZ_STATE_INTACT, KZ_STATE_DAMAGED };
+enum [[nodiscard]] kz_state_check { KZ_STATE_CHECKING, KZ_STATE_INTACT, KZ_STATE_DAMAGED };
 
 /* Checks the next COUNT records. Entries may be applied between two calls. After KZ_STATE_INTACT,
  * the next call begins another pass. */

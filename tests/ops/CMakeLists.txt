@@ -11,6 +11,7 @@ if(TARGET kezekd)
 endif()
 add_test(NAME docs_installed COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_installed_docs.py)
 
+add_test(NAME compiler_safety COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_compiler_safety.py)
 add_test(NAME dependencies COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_dependencies.py)
 set_tests_properties(dependencies PROPERTIES LABELS release)
 add_test(NAME line_ends COMMAND python3 ${CMAKE_CURRENT_SOURCE_DIR}/test_line_ends.py)

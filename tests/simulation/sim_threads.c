@@ -208,7 +208,7 @@ static void interrupt_writes(struct kz_sim *sim, struct kz_sim_node *node)
     if (order == NULL || node->disk.full || node->disk.log == NULL) return;
 
     kz_sim_medium_cut_after(node->disk.medium, (unsigned)kz_sim_random(sim, 3));
-    kz_sim_disk_write(&node->disk, &order->write);
+    (void)kz_sim_disk_write(&node->disk, &order->write);
 }
 
 void kz_sim_threads_interrupt(struct kz_sim *sim, struct kz_sim_node *node)

@@ -247,13 +247,14 @@ static void add_line(struct load *load, const char *text, size_t text_size)
 
     size_t size = read_record(load, text, text_size, record, &generated);
     if (size == 0) return;
-    struct loaded_line *line = malloc(sizeof *line + size + KZ_TRAILER_SIZE_MAX);
+    size_t capacity = size + KZ_TRAILER_SIZE_MAX;
+    struct loaded_line *line = malloc(sizeof *line + capacity);
     if (line == NULL) {
         kz_load_report_malformed(load, "out of memory");
         return;
     }
     *line = (struct loaded_line){load, .number = load->lines, .is_request_generated = generated,
-                                 .record_size = size};
+                                 .record_size = size, .record_capacity = capacity};
     memcpy(line->record, record, size);
     load->batch[load->batch_count++] = line;
     if (load->batch_count == LOAD_BATCH_MAX) send_batch(load);

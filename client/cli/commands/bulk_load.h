@@ -92,7 +92,8 @@ struct loaded_line {
     bool stops_load; /* True if it was not completed, so that no later line may be written. */
     struct kezek_outcome outcome;
     size_t record_size;
-    uint8_t record[]; /* The command, with room for a signature. */
+    size_t record_capacity; /* It leaves room for a signature. */
+    uint8_t record[] __attribute__((counted_by(record_capacity)));
 };
 
 /* Notes the references of ENTRY, which is on the last line read. A dry run also checks ranges. */

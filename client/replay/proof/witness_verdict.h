@@ -31,7 +31,7 @@ struct kz_tree_comparison {
     int64_t last_time_s;
 };
 
-enum kz_witnessed_outcome {
+enum [[nodiscard]] kz_witnessed_outcome {
     KZ_WITNESSED,            /* At least one witness counts, and as many as are required. */
     KZ_WITNESSED_BY_TOO_FEW, /* Fewer count than are required, or none. */
     /* Enough count, but the last witnessed entry is older than the policy allows, or is dated in

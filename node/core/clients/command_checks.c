@@ -133,13 +133,14 @@ static struct kz_answer defer(struct kz_core *core, const struct kz_proposal *pr
     uint64_t index = kz_driver_commit_index(core->driver);
     if (reason == REPEATS || (reason == UNCONFIRMED && depends_on_flight(core, given, entry)))
         index = proposal->last_index;
-    struct kz_deferred *deferred =
-        kz_alloc_resize(NULL, sizeof(*deferred) + KZ_CODE_SIZE + given->size);
+    size_t size = KZ_CODE_SIZE + given->size;
+    struct kz_deferred *deferred = kz_alloc_resize(NULL, sizeof(*deferred) + size);
     *deferred = (struct kz_deferred){.submitted = command->submitted,
                                      .round = kz_reads_request_round(core),
                                      .index = index,
                                      .repeats = reason == REPEATS,
-                                     .is_unchecked = reason == UNCHECKED};
+                                     .is_unchecked = reason == UNCHECKED,
+                                     .size = size};
     struct kz_command *kept = &deferred->submitted.command;
     if (given->code != NULL) kept->code = memcpy(deferred->bytes, given->code, KZ_CODE_SIZE);
     kept->record = memcpy(deferred->bytes + KZ_CODE_SIZE, given->record, given->size);

@@ -26,7 +26,7 @@ struct kz_read {
     /* The size of the query in `body`. It is 0 if this read has no query, because
      * kz_reads_check_ledger_end() queued it only to wait for the leader's commit index. */
     size_t size;
-    uint8_t body[];
+    uint8_t body[] __attribute__((counted_by(size)));
 };
 
 /* A follower's request for the read index, as the leader stores it. The read index is the commit

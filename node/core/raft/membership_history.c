@@ -38,6 +38,7 @@ bool kz_memberships_append(struct kz_memberships *memberships, uint64_t index,
     struct kz_held_membership *held = kz_alloc_zeroed(sizeof *held + size);
     struct kz_entry entry;
 
+    held->record_size = size;
     memcpy(held->record, record, size);
     if (kz_record_decode(held->record, size, &entry) != KZ_OK || entry.type != KZ_MEMBERSHIP) {
         free(held);

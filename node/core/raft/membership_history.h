@@ -24,7 +24,8 @@ struct kz_held_membership {
     bool is_committed; /* True if the entry is known to be committed. */
     /* The decoded membership. Its strings point into `record`. */
     struct kz_membership_fields fields;
-    uint8_t record[];
+    size_t record_size;
+    uint8_t record[] __attribute__((counted_by(record_size)));
 };
 
 struct kz_memberships {

@@ -20,9 +20,10 @@ struct load_job {
     struct kz_fault fault; /* The location of the corruption, if `status` is KZ_CORRUPT. */
     struct kz_error error;
     struct kz_batch *batch;
+    uint32_t result_capacity;
     /* One byte for each entry that is read: the stored outcome of applying that entry. The array is
      * empty unless the request asks for these results. */
-    uint8_t results[];
+    uint8_t results[] __attribute__((counted_by(result_capacity)));
 };
 
 /* Finds the corruption that made the ledger read LOAD fail, and stores its location in LOAD->fault.
@@ -84,10 +85,11 @@ static void on_loaded(void *context, struct kz_job *job)
 
 void kz_ledger_reader_submit(struct kz_ledger_reader *loader, const struct kz_load_request *request)
 {
-    struct load_job *load =
-        kz_alloc_zeroed(sizeof *load + (request->with_results ? request->count_max : 0));
+    uint32_t capacity = request->with_results ? request->count_max : 0;
+    struct load_job *load = kz_alloc_zeroed(sizeof *load + capacity);
 
     load->request = *request;
+    load->result_capacity = capacity;
     kz_worker_submit(&loader->worker, &load->job, read_entries, on_loaded);
 }
 

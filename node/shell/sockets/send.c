@@ -13,7 +13,8 @@
 struct queued_write {
     uv_write_t request;
     size_t size;
-    uint8_t bytes[]; /* The bytes that the socket did not accept at once. */
+    /* The bytes that the socket did not accept at once. */
+    uint8_t bytes[] __attribute__((counted_by(size)));
 };
 
 struct marks {
@@ -67,10 +68,9 @@ static void on_written(uv_write_t *request, int status)
 static void queue(struct link *link, const uint8_t *bytes, size_t size)
 {
     struct queued_write *write = kz_alloc_resize(NULL, sizeof *write + size);
-    uv_buf_t rest = uv_buf_init((char *)write->bytes, (unsigned)size);
 
     write->size = size;
-    memcpy(write->bytes, bytes, size);
+    uv_buf_t rest = uv_buf_init(memcpy(write->bytes, bytes, size), (unsigned)size);
     link->sockets->metrics.queued_writes++;
     if (uv_write(&write->request, (uv_stream_t *)&link->tcp, &rest, 1, on_written) != 0) {
         free(write);

@@ -4,12 +4,12 @@
 cmake_minimum_required(VERSION 4.4)
 project(libraft LANGUAGES C)
 
+include(../KezekHardening.cmake)
 include(../KezekRaft.cmake)
 if(missing)
     message(FATAL_ERROR "This build needs ${missing}")
 endif()
 set_target_properties(kz_raft PROPERTIES OUTPUT_NAME raft POSITION_INDEPENDENT_CODE ON)
-target_compile_options(kz_raft PRIVATE -fstack-protector-strong -D_FORTIFY_SOURCE=2)
 
 file(WRITE ${PROJECT_BINARY_DIR}/raft.pc "libdir=\${pcfiledir}/..
 includedir=\${pcfiledir}/../../include

@@ -67,7 +67,7 @@ static void a_repeat_in_flight_waits_for_the_first(void **state)
         uint16_t count;
         kz_sim_run(&sim, 1);
         while (kz_sim_take(&client, KZ_MESSAGE_RESULTS, &frame)) {
-            kz_results_decode(&frame, &answer, 1, &count);
+            assert_int_equal(kz_results_decode(&frame, &answer, 1, &count), KZ_OK);
             for (int t = 0; t < 3; t++)
                 if (frame.tag == tags[t]) answers[t] = answer;
             came++;

@@ -191,7 +191,7 @@ static void append_membership(const char *client)
         assert_int_equal(disk->applied, disk->last);
         struct kz_write_request order = {
             .batch = batch, .result_first = disk->last + 1, .results = results, .result_count = 1};
-        kz_sim_disk_write(disk, &order);
+        assert_int_equal(kz_sim_disk_write(disk, &order), KZ_OK);
         kz_batch_release(batch);
     }
 }

@@ -210,7 +210,7 @@ static void a_long_ledger_is_replayed_by_strides(void **state)
         kz_sim_crash(&sim, id);
         struct kz_write_request order = {
             .batch = batch, .result_first = first, .results = results, .result_count = 8500};
-        kz_sim_disk_write(&sim.nodes[id].disk, &order);
+        assert_int_equal(kz_sim_disk_write(&sim.nodes[id].disk, &order), KZ_OK);
     }
     kz_batch_release(batch);
     kz_sim_start_all(&sim);

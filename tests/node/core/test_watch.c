@@ -267,10 +267,12 @@ static void what_does_not_fit_waits_until_it_has_drained(void **state)
     for (uint64_t id = 1; id <= 3; id++) {
         kz_sim_crash(&sim, id);
         assert_int_equal(sim.nodes[id].disk.last, first - 1);
-        kz_sim_disk_write(&sim.nodes[id].disk, &(struct kz_write_request){.batch = batch,
-                                                                          .result_first = first,
-                                                                          .results = results,
-                                                                          .result_count = COUNT});
+        assert_int_equal(kz_sim_disk_write(&sim.nodes[id].disk,
+                                           &(struct kz_write_request){.batch = batch,
+                                                                      .result_first = first,
+                                                                      .results = results,
+                                                                      .result_count = COUNT}),
+                         KZ_OK);
     }
     kz_batch_release(batch);
     kz_sim_start_all(&sim);

@@ -190,7 +190,7 @@ static void on_frame(struct kz_core *core, struct kz_update *update, const struc
         break;
     case HALT:
         update->halted = true;
-        kz_error_set(&update->halt, KZ_CORRUPT, "entry 7 differs from what was written");
+        (void)kz_error_set(&update->halt, KZ_CORRUPT, "entry 7 differs from what was written");
         break;
     case CLOSE:
         answer(core, update, event->link, CLOSE, frame->tag, NULL, 0);

@@ -242,7 +242,7 @@ static void act(struct run *run)
         run->numbers[i] = town_application(&run->town, category);
     } else {
         entry = random_action(run, family->number);
-        town_apply(&run->town, entry);
+        (void)town_apply(&run->town, entry);
     }
     check(run, &entry);
 }
@@ -285,7 +285,8 @@ static void play(uint32_t rules, bool by_wishes, uint32_t seed, struct tally *ta
     run.policy.first_priority = ratios[seed % COUNT_OF(ratios)][0];
     run.policy.general = ratios[seed % COUNT_OF(ratios)][1];
     run.policy.by_wishes = by_wishes ? KZ_SETTING_ON : KZ_SETTING_OFF;
-    town_apply(&run.town, (struct kz_entry){KZ_VERSION_ENTRY, .version = {rules}});
+    assert_int_equal(town_apply(&run.town, (struct kz_entry){KZ_VERSION_ENTRY, .version = {rules}}),
+                     KZ_RESULT_OK);
     assert_int_equal(town_apply(&run.town, (struct kz_entry){KZ_POLICY, .policy = run.policy}),
                      KZ_RESULT_OK);
     run.now = take_snapshot(&run);

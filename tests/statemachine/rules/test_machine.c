@@ -138,12 +138,12 @@ static void what_is_too_old_is_forgotten_two_at_a_time(void **state)
     struct kz_entry entry = town_entry(KZ_WITHDRAW);
     for (uint8_t i = 1; i <= 7; i++) {
         entry.request[0] = i;
-        town_apply(&town, entry);
+        (void)town_apply(&town, entry); /* A refused request is remembered too. */
     }
     town.time += 400 * DAY + 1;
     static const uint64_t left[] = {5, 3, 1, 0, 0};
     for (size_t i = 0; i < sizeof left / sizeof *left; i++) {
-        town_apply(&town, town_entry(KZ_BARRIER));
+        assert_int_equal(town_apply(&town, town_entry(KZ_BARRIER)), KZ_RESULT_OK);
         kz_machine_metrics(town.machine, &figures);
         assert_int_equal(figures.requests, left[i]);
         assert_null(kz_check(town.machine));
@@ -186,7 +186,7 @@ static struct town busy_town(void)
     struct kz_entry day = town_entry(KZ_CALENDAR);
     day.calendar = (struct kz_calendar_fields){MONDAY + 2, false};
     day.request[0] = 9;
-    town_apply(&town, day);
+    assert_int_equal(town_apply(&town, day), KZ_RESULT_OK);
     town_vacancy(&town, 1, 3);
     town_vacancy(&town, 2, 2);
     town_set_hour(&town, 0, 18);
@@ -258,7 +258,7 @@ static void the_digest_does_not_depend_on_the_seed(void **state)
         struct kz_entry entry = town_entry(KZ_TERRITORY);
         entry.territory = (struct kz_territory_fields){1, {"Town", 4}, 0};
         entry.request[3] = 1;
-        town_apply(&town, entry);
+        assert_int_equal(town_apply(&town, entry), KZ_RESULT_OK);
         for (int i = 0; i < 50; i++)
             (void)town_application(&town, KZ_GENERAL);
         digest_of(town.machine, digests[seed]);

@@ -270,7 +270,8 @@ static void renew_family(struct outlook_run *run, struct outlook_family *family)
     uint64_t *children = family->children;
 
     for (unsigned i = 0; i < family->count; i++)
-        town_apply(&run->town, (struct kz_entry){KZ_WITHDRAW, .application_only = {children[i]}});
+        (void)town_apply(&run->town,
+                         (struct kz_entry){KZ_WITHDRAW, .application_only = {children[i]}});
     family->count = 1 + draw(run, KZ_SIBLINGS_MAX);
     for (unsigned i = 0; i < family->count; i++)
         children[i] = town_application(&run->town, categories[draw(run, COUNT_OF(categories))]);
@@ -299,7 +300,7 @@ static void act_as_family(struct outlook_run *run)
         entry.postpone.until = (int32_t)(run->town.time / DAY + 1 + draw(run, 3));
     for (unsigned i = 0; i < family->count; i++) {
         entry.application_only.application = family->children[i];
-        if (is_for_all || i == chosen) town_apply(&run->town, entry);
+        if (is_for_all || i == chosen) (void)town_apply(&run->town, entry);
     }
     if (draw(run, 30) == 0) renew_family(run, family);
 }

@@ -62,7 +62,7 @@ static void applications_are_walked_in_order_of_number(void **state)
     for (int i = 0; i < 200; i++) {
         numbers[i] = town_application(&town, KZ_GENERAL);
         for (int j = 0; j < i % 5 * 20; j++)
-            town_apply(&town, town_entry(KZ_BARRIER));
+            assert_int_equal(town_apply(&town, town_entry(KZ_BARRIER)), KZ_RESULT_OK);
     }
     uint64_t at = 0;
     for (int i = 0; i < 200; i++) {

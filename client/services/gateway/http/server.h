@@ -130,7 +130,7 @@ void kz_exchange_respond(struct kz_exchange *exchange, const struct kz_http_resp
 
 /* ---- Streams ---- */
 
-enum kz_stream_admission {
+enum [[nodiscard]] kz_stream_admission {
     KZ_STREAM_ADMITTED,
     KZ_STREAM_ADDRESS_FULL, /* The address has reached `connections_per_address_max`. */
     KZ_STREAM_FULL, /* All streams are taken, and no other address has more than its share. */

@@ -10,7 +10,8 @@
 
 struct chunk {
     uv_write_t write;
-    char bytes[];
+    size_t size;
+    char bytes[] __attribute__((counted_by(size)));
 };
 
 static void on_chunk_written(uv_write_t *write, int status)
@@ -77,6 +78,7 @@ bool kz_exchange_send(struct kz_exchange *exchange, const char *bytes, size_t si
         return false;
     }
     struct chunk *chunk = kz_allocator_system.allocate(NULL, sizeof *chunk + size);
+    chunk->size = size;
     memcpy(chunk->bytes, bytes, size);
     chunk->write.data = chunk;
     uv_buf_t buffer = uv_buf_init(chunk->bytes, (unsigned)size);

@@ -59,7 +59,7 @@ struct kz_witness_response {
     int64_t retry_after_s; /* The pause that the header Retry-After asks for, or 0. */
 };
 
-enum kz_witness_outcome {
+enum [[nodiscard]] kz_witness_outcome {
     KZ_WITNESS_OUTCOME_COSIGNED,
     KZ_WITNESS_OUTCOME_REPEAT, /* The witness has corrected the old size. */
     KZ_WITNESS_OUTCOME_FAILED,

@@ -32,7 +32,7 @@ struct push_delivery {
     kz_delivery_callback sent;
     void *data;
     size_t body_size;
-    uint8_t body[];
+    uint8_t body[] __attribute__((counted_by(body_size)));
 };
 
 struct kz_push {

@@ -47,7 +47,7 @@ static void a_change_comes_back(void **state)
         is_exactly_one_message(&writer, takes_change);
 
         struct kz_frame frame = parsed(&writer);
-        kz_change_decode(&frame, &again);
+        assert_int_equal(kz_change_decode(&frame, &again), KZ_OK);
         assert_int_equal(again.what, changes[i].what);
         assert_memory_equal(again.key, changes[i].key, KZ_PUBLIC_KEY_SIZE);
         assert_int_equal(again.node, changes[i].node);
@@ -115,7 +115,7 @@ static void what_became_of_a_change_comes_back(void **state)
     kz_changed_encode(&writer, TAG, &changed);
     is_exactly_one_message(&writer, takes_changed);
     struct kz_frame frame = parsed(&writer);
-    kz_changed_decode(&frame, &again);
+    assert_int_equal(kz_changed_decode(&frame, &again), KZ_OK);
     assert_int_equal(again.code, changed.code);
     assert_int_equal(again.result, changed.result);
     assert_int_equal(again.reason, changed.reason);

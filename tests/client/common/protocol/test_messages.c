@@ -60,7 +60,7 @@ static void hello_comes_back(void **state)
     is_one_greeting(&writer, takes_hello);
 
     struct kz_frame frame = parsed(&writer);
-    kz_hello_decode(&frame, &again);
+    assert_int_equal(kz_hello_decode(&frame, &again), KZ_OK);
     assert_memory_equal(&again, &hello, sizeof(hello));
 }
 
@@ -85,7 +85,7 @@ static void welcome_comes_back(void **state)
     is_one_greeting(&writer, takes_welcome);
 
     struct kz_frame frame = parsed(&writer);
-    kz_welcome_decode(&frame, &again);
+    assert_int_equal(kz_welcome_decode(&frame, &again), KZ_OK);
     assert_memory_equal(again.cluster, welcome.cluster, KZ_ID_SIZE);
     assert_int_equal(again.node, 3);
     assert_int_equal(again.leader, 2);
@@ -113,7 +113,7 @@ static void goodbye_comes_back_cut_to_its_bound(void **state)
     kz_goodbye_encode(&writer, 0, "the frame is malformed");
     is_exactly_one_message(&writer, takes_goodbye);
     struct kz_frame frame = parsed(&writer);
-    kz_goodbye_decode(&frame, &again);
+    assert_int_equal(kz_goodbye_decode(&frame, &again), KZ_OK);
     assert_memory_equal(again.bytes, "the frame is malformed", again.size);
 
     writer = fresh();
@@ -156,7 +156,7 @@ static void commands_come_back_in_order(void **state)
     static const char *const records[] = {"first", "", "third!"};
     struct kz_frame frame = parsed(&writer);
     struct kz_command_reader reader;
-    kz_submit_decode(&frame, &reader);
+    assert_int_equal(kz_submit_decode(&frame, &reader), KZ_OK);
     struct kz_command command;
     for (size_t i = 0; i < 3; i++) {
         assert_true(kz_command_next(&reader, &command));
@@ -188,7 +188,7 @@ static void a_family_s_code_comes_back_behind_its_command(void **state)
     struct kz_frame frame = parsed(&writer);
     struct kz_command_reader reader;
     struct kz_command command;
-    kz_submit_decode(&frame, &reader);
+    assert_int_equal(kz_submit_decode(&frame, &reader), KZ_OK);
     const uint8_t *flag = frame.body + 4 + 2;
     for (size_t i = 0; i < 3; i++) {
         assert_true(kz_command_next(&reader, &command));
@@ -460,7 +460,7 @@ static void entries_come_back_in_order(void **state)
     uint64_t term;
     uint8_t result;
     uint16_t size;
-    kz_entries_decode(&frame, &reader);
+    assert_int_equal(kz_entries_decode(&frame, &reader), KZ_OK);
     assert_int_equal(reader.first_index, 41);
     assert_int_equal(reader.count, 2);
     assert_memory_equal(kz_entries_next(&reader, &term, &result, &size), "one", 3);

@@ -104,7 +104,9 @@ static void long_lists_of_applications_reserve_only_their_size(void **state)
     static uint64_t all[LISTED];
     struct town town = town_create();
 
-    town_apply(&town, (struct kz_entry){KZ_VERSION_ENTRY, .version = {kz_rules_known()}});
+    assert_int_equal(
+        town_apply(&town, (struct kz_entry){KZ_VERSION_ENTRY, .version = {kz_rules_known()}}),
+        KZ_RESULT_OK);
     for (uint32_t i = 0; i < LISTED; i++)
         all[i] = town_application(&town, KZ_GENERAL);
     expect_pages(
