@@ -10,29 +10,39 @@
 #define LAUNCH_WAIT_MS 2000
 #define START_WAIT_MS  10000
 #define POLL_MS        20
+/* The wait is short if no cluster is named, because the user may only have forgotten to name one.
+ */
+#define UNNAMED_WAIT_MS 1000
 
 static struct kz_trial_directory trial;
 
 /* Waits for the trial node: up to LAUNCH_MS for the first sign of it, and up to START_MS in all.
- * Reports an error and returns false if it does not run by then. */
-static bool wait_for_node(uint32_t launch_ms, uint32_t start_ms)
+ * Returns false if it does not run by then. */
+static bool wait_for_node(uint32_t launch_ms, uint32_t start_ms, struct kz_error *error)
+{
+    for (uint32_t waited_ms = 0;; waited_ms += POLL_MS) {
+        enum kz_status status = kz_trial_directory_probe(&trial, error);
+        if (status == KZ_OK) return true;
+        if (status == KZ_IO || waited_ms >= (status == KZ_NOT_FOUND ? launch_ms : start_ms))
+            return false;
+        (void)usleep(POLL_MS * 1000);
+    }
+}
+
+/* Like wait_for_node(), but reports the error. */
+static bool require_node(uint32_t launch_ms, uint32_t start_ms)
 {
     struct kz_error error;
 
-    for (uint32_t waited_ms = 0;; waited_ms += POLL_MS) {
-        enum kz_status status = kz_trial_directory_probe(&trial, &error);
-        if (status == KZ_OK) return true;
-        if (status == KZ_IO || waited_ms >= (status == KZ_NOT_FOUND ? launch_ms : start_ms)) break;
-        (void)usleep(POLL_MS * 1000);
-    }
+    if (wait_for_node(launch_ms, start_ms, &error)) return true;
     (void)kz_cli_fail(EXIT_USAGE, "%s", error.text);
     return false;
 }
 
 const struct kz_trial_directory *kz_cli_find_trial_node(uint32_t timeout_ms)
 {
-    bool is_running = timeout_ms != 0 ? wait_for_node(timeout_ms, timeout_ms)
-                                      : wait_for_node(LAUNCH_WAIT_MS, START_WAIT_MS);
+    bool is_running = timeout_ms != 0 ? require_node(timeout_ms, timeout_ms)
+                                      : require_node(LAUNCH_WAIT_MS, START_WAIT_MS);
     return is_running ? &trial : NULL;
 }
 
@@ -59,9 +69,9 @@ bool kz_cli_choose_cluster(const struct cli *cli, const char **out_cluster_file,
         bool is_trial = kz_trial_directory_locate(&trial, NULL) == KZ_OK &&
                         strcmp(cluster_file, trial.cluster_file) == 0;
         uint32_t wait_ms = cli->timeout_ms != 0 ? cli->timeout_ms : START_WAIT_MS;
-        if (is_trial && !wait_for_node(wait_ms, wait_ms)) return false;
+        if (is_trial && !require_node(wait_ms, wait_ms)) return false;
     } else if (cli->is_cluster_implied && kz_configured_cluster() == NULL &&
-               kz_trial_directory_probe(&trial, NULL) == KZ_OK) {
+               wait_for_node(UNNAMED_WAIT_MS, UNNAMED_WAIT_MS, NULL)) {
         cluster_file = trial.cluster_file;
     }
     *out_cluster_file = cluster_file;
