@@ -5,6 +5,7 @@
 
 #include "client/audit/audit.h"
 #include "statemachine/base/arena.h"
+#include "statemachine/base/uninitialized.h"
 
 #include <inttypes.h>
 #include <sys/random.h>
@@ -89,7 +90,7 @@ static enum kz_status apply_chunk(const struct kz_replay *replay,
                                   const struct kz_read_ahead_chunk *chunk,
                                   struct kz_machine *machine, struct kz_error *error)
 {
-    struct kz_entry entries[AHEAD];
+    KZ_UNINITIALIZED struct kz_entry entries[AHEAD];
     enum kz_status status = KZ_OK;
     if (replay->before_chunk != NULL) replay->before_chunk(replay->context, chunk);
     for (uint32_t from = 0; from < chunk->batch->count && status == KZ_OK;) {

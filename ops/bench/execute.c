@@ -4,11 +4,12 @@
 #include "ops/bench/execute.h"
 
 #include "statemachine/base/assert.h"
+#include "statemachine/base/uninitialized.h"
 
 bool execute_group(struct kz_machine *machine, const uint8_t *const *records, const uint32_t *sizes,
                    uint32_t count, uint8_t *out_results)
 {
-    struct kz_entry entries[EXECUTE_MAX];
+    KZ_UNINITIALIZED struct kz_entry entries[EXECUTE_MAX];
     uint64_t next = kz_machine_applied(machine) + 1;
     uint32_t decoded = 0;
 

@@ -10,6 +10,7 @@
 
 #include "statemachine/base/assert.h"
 #include "statemachine/base/bytes.h"
+#include "statemachine/base/uninitialized.h"
 #include "statemachine/record/schema.h"
 
 #include <assert.h>
@@ -257,7 +258,7 @@ enum kz_status kz_record_decode(const uint8_t *record, size_t size, struct kz_en
         kz_reader_init(record + KZ_RECORD_HEADER_SIZE, schema->record_size - KZ_RECORD_HEADER_SIZE);
     struct kz_reader tail =
         kz_reader_init(record + schema->record_size, size - schema->record_size);
-    struct kz_entry entry;
+    KZ_UNINITIALIZED struct kz_entry entry;
     memset(&entry, 0, schema->entry_size);
     entry.type = type;
     entry.record = record;

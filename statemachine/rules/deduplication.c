@@ -9,6 +9,7 @@
  * its time.
  */
 #include "statemachine/base/bytes.h"
+#include "statemachine/base/uninitialized.h"
 #include "statemachine/rules/internal.h"
 
 #include <string.h>
@@ -26,7 +27,7 @@
  */
 static void fingerprint(const struct kz_entry *entry, uint8_t out[static KZ_FINGERPRINT_SIZE])
 {
-    uint8_t encoded[KZ_RECORD_SIZE_MAX];
+    KZ_UNINITIALIZED uint8_t encoded[KZ_RECORD_SIZE_MAX];
     const uint8_t *record = entry->record != NULL ? entry->record : encoded;
     size_t size = entry->record != NULL ? entry->record_size
                                         : kz_record_encode(entry, encoded, sizeof encoded);

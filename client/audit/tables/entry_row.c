@@ -6,6 +6,7 @@
 #include "client/common/json/field_text.h"
 #include "client/common/json/json_writer.h"
 #include "client/replay/report/entry_summary.h"
+#include "statemachine/base/uninitialized.h"
 #include "statemachine/record/evidence.h"
 #include "statemachine/record/key_fingerprint.h"
 
@@ -81,7 +82,7 @@ static char *put_fields(char *out, struct kz_entry_rows *rows, const struct kz_r
     bool is_accepted = step->result == KZ_RESULT_OK;
     struct kz_territory_fields fields;
     struct kz_policy_fields policy;
-    char json[KZ_LINE_SIZE_MAX];
+    KZ_UNINITIALIZED char json[KZ_LINE_SIZE_MAX];
     char *end = json;
 
     /* Checkpoints are most of a small town's ledger, and their hashes answer no question. */

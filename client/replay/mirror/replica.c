@@ -6,6 +6,7 @@
 #include "client/replay/history/feed_rows.h"
 #include "client/replay/history/wish_and_place_rows.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/uninitialized.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -205,7 +206,7 @@ enum kz_status kz_replica_take(struct kz_replica *replica, const struct kz_batch
                                const uint8_t *results, const uint8_t (*leaves)[KZ_LEAF_HASH_SIZE],
                                uint32_t *out_taken, struct kz_error *error)
 {
-    struct kz_entry entries[PREFETCH_COUNT];
+    KZ_UNINITIALIZED struct kz_entry entries[PREFETCH_COUNT];
     enum kz_status decoded = KZ_OK;
     enum kz_status status = KZ_OK;
     const struct pending_leaves pending = {replica->tiles, leaves};

@@ -19,6 +19,7 @@
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
 #include "statemachine/base/infallible_allocation.h"
+#include "statemachine/base/uninitialized.h"
 
 /* The interval between two log messages about the progress of a long replay. */
 #define PROGRESS_MS 2000
@@ -55,7 +56,7 @@ static void keep_tail(struct kz_startup_replay *replay, struct kz_batch *batch)
 /* Applies BATCH, and halts the node unless the state machine returns the stored RESULTS. */
 static void replay_batch(struct kz_core *core, const struct kz_batch *batch, const uint8_t *results)
 {
-    struct kz_entry entries[KZ_DECODE_AHEAD];
+    KZ_UNINITIALIZED struct kz_entry entries[KZ_DECODE_AHEAD];
     for (uint32_t i = 0; i < batch->count; i++) {
         uint64_t index = batch->first_index + i;
         uint32_t at = i % KZ_DECODE_AHEAD;

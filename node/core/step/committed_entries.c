@@ -10,6 +10,7 @@
 #include "node/core/raft/driver.h"
 #include "node/core/state.h"
 #include "statemachine/base/assert.h"
+#include "statemachine/base/uninitialized.h"
 
 /* Applies entry I of BATCH. Returns false if the node halted. */
 static bool apply_one(struct kz_core *core, const struct kz_batch *batch, uint32_t i,
@@ -30,7 +31,7 @@ static bool apply_one(struct kz_core *core, const struct kz_batch *batch, uint32
 static void apply_run(struct kz_core *core, const struct kz_batch *batch, uint32_t from,
                       uint32_t to)
 {
-    struct kz_entry entries[KZ_DECODE_AHEAD];
+    KZ_UNINITIALIZED struct kz_entry entries[KZ_DECODE_AHEAD];
     while (from < to) {
         uint32_t count = kz_apply_decode(core, batch, from, to, entries);
         if (count == 0) return;
