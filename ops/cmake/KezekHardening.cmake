@@ -8,7 +8,7 @@ if(CMAKE_BUILD_TYPE MATCHES "^(Release|RelWithDebInfo|MinSizeRel|None)$" AND NOT
     # Only level 3 checks the sizes in `counted_by`. -fhardened would leave a distribution's level 2 in force.
     list(APPEND KZ_HARDENING -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
     if(CMAKE_C_COMPILER_ID STREQUAL GNU)
-        list(APPEND KZ_HARDENING -fhardened -Wno-hardened)
+        list(APPEND KZ_HARDENING "SHELL:-fhardened -Wno-hardened")
     else()
         list(APPEND KZ_HARDENING -fstack-clash-protection -ftrivial-auto-var-init=zero)
     endif()
