@@ -72,15 +72,26 @@ void kz_libraft_return_to_pre_vote(struct raft *raft)
     raft->candidate_state.disrupt_leader = false;
 }
 
+/* A follower acknowledges a finished write if it has a leader's address, whatever that leader's id
+ * is (sendAppendEntriesResult). Without an id, it would send the response to node 0.
+ *
+ * Test: a_write_that_ends_after_the_leader_was_forgotten_is_not_acknowledged */
+static void forget_leader_address(struct raft *raft)
+{
+    raft_free(raft->follower_state.current_leader.address);
+    raft->follower_state.current_leader.address = NULL;
+}
+
 /* A follower refuses to vote while it remembers a leader (recvRequestVote), and forgets the leader
  * only when it becomes a candidate (convertClearFollower). A standby never does, so it would refuse
- * forever. The leader's address can stay, because libraft replaces or frees it later.
+ * forever.
  *
  * Test: a_standby_votes_once_its_leader_is_silent_but_stays_a_standby */
 void kz_libraft_forget_leader(struct raft *raft)
 {
     KZ_ASSERT(raft->state == RAFT_FOLLOWER);
     raft->follower_state.current_leader.id = 0;
+    forget_leader_address(raft);
 }
 
 /* The driver needs to know for how long a follower's leader has been silent. raft_timeout() returns

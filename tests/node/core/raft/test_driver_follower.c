@@ -41,6 +41,16 @@ static void entries_are_acknowledged_only_when_they_are_durable(void **state)
     check_response(1, 0, 10);
 }
 
+static void a_write_that_ends_after_the_leader_was_forgotten_is_not_acknowledged(void **)
+{
+    follow();
+    kz_driver_suspend(kz_alone.driver, true);
+    kz_driver_suspend(kz_alone.driver, false);
+    kz_alone_stored_all();
+    assert_int_equal(kz_driver_stored_index(kz_alone.driver), 10);
+    assert_int_equal(kz_alone.to[1].count, 0); /* The fixture refuses a frame to node 0. */
+}
+
 static void a_write_that_was_already_reported_changes_nothing(void **state)
 {
     (void)state;
@@ -323,6 +333,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         KZ_ALONE_TEST(entries_are_acknowledged_only_when_they_are_durable),
+        KZ_ALONE_TEST(a_write_that_ends_after_the_leader_was_forgotten_is_not_acknowledged),
         KZ_ALONE_TEST(a_write_that_was_already_reported_changes_nothing),
         KZ_ALONE_TEST(a_new_leader_is_told_only_of_entries_that_match_its_log),
         KZ_ALONE_TEST(a_write_whose_entries_were_replaced_is_not_acknowledged),
