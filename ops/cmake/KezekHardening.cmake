@@ -6,7 +6,7 @@ set(KZ_HARDENING -fstack-protector-strong)
 # Debian's tools build the package with the type None.
 if(CMAKE_BUILD_TYPE MATCHES "^(Release|RelWithDebInfo|MinSizeRel|None)$" AND NOT KZ_SANITIZE)
     # Only level 3 checks the sizes in `counted_by`. -fhardened would leave a distribution's level 2 in force.
-    list(APPEND KZ_HARDENING -U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3)
+    list(APPEND KZ_HARDENING "SHELL:-U_FORTIFY_SOURCE -D_FORTIFY_SOURCE=3")
     if(CMAKE_C_COMPILER_ID STREQUAL GNU)
         list(APPEND KZ_HARDENING "SHELL:-fhardened -Wno-hardened")
     else()

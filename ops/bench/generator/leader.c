@@ -16,7 +16,7 @@
 #define NODES               3
 #define CHECKPOINT_DELAY_MS 5000
 #define DUE_MAX             512
-/* Release 0.6.0 knows these rules, so that it can be measured on the same ledger. */
+/* The last release knows these rules, so that it can be measured on the same ledger. */
 #define RULES KZ_RULES_WITH_RENEWAL
 
 const uint8_t leader_cluster[KZ_ID_SIZE] = {1};
