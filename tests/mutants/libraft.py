@@ -80,7 +80,7 @@ MUTANTS = [
 
 TEST_OF = dict(mutant[0].split(": ") for mutant in MUTANTS)
 PROGRAM_OF = {test: file.stem for file in TESTS.glob("test_*.c")
-              for test in re.findall(r"^static void\s(\w+)\(void \*\*state\)", file.read_text(), re.MULTILINE)}
+              for test in re.findall(r"^static void\s(\w+)\(void \*\*", file.read_text(), re.MULTILINE)}
 PROGRAMS = sorted({PROGRAM_OF[test] for test in TEST_OF.values() if test in PROGRAM_OF})
 
 
