@@ -188,8 +188,10 @@ class Visitors:
         self.outside = outside
         self.child_count = 0
 
-    def request(self, path: str, body: object = None, code: portal.Code | None = None, key: str | None = None):
+    def request(self, path: str, body: object = None, code: portal.Code | None = None, key: str | None = None,
+                seen: int = 0):
         headers = {"Content-Type": "application/json", "Idempotency-Key": key or secrets.token_hex(16),
+                   **({"Kezek-Index": str(seen)} if seen else {}),
                    **({"Authorization": f"Receipt {code.digits}"} if code else {})}
         status, _, text = self.outside.https(DOMAIN, f"/api/v1/{path}", "GET" if body is None else "POST",
                                              None if body is None else json.dumps(body), headers)
@@ -224,7 +226,9 @@ class Visitors:
 
         def try_once():
             """Returns None while the notifier's mirror does not have the application yet."""
-            status, body = self.request(path, {"way": "mail", "address": child.address, "language": "kk"}, child.code)
+            # A further portal passes this request to the first one, whose gateway may not have the application either.
+            status, body = self.request(path, {"way": "mail", "address": child.address, "language": "kk"}, child.code,
+                                        seen=child.application)
             return None if status == 503 and body["type"] == "busy" else (status, body)
 
         status, body = cluster.wait_for(try_once, what="the notifier's mirror")
