@@ -37,8 +37,8 @@ static struct state run(uint32_t rules, uint8_t trial, int32_t trial_days, enum 
     struct kz_territory_fields territory = {.territory = 1, .name = {"T", 1}};
     struct state state = {.policy.type = KZ_POLICY};
 
-    apply(machine, 1, (struct kz_entry){.type = KZ_VERSION_ENTRY, .version.rules = rules});
-    apply(machine, 2, (struct kz_entry){.type = KZ_TERRITORY, .territory = territory});
+    (void)apply(machine, 1, (struct kz_entry){.type = KZ_VERSION_ENTRY, .version.rules = rules});
+    (void)apply(machine, 2, (struct kz_entry){.type = KZ_TERRITORY, .territory = territory});
     kz_machine_territory(machine, 1, &territory, &state.policy.policy);
     struct kz_entry change = state.policy;
     change.policy.SWITCH = trial;
