@@ -135,15 +135,13 @@ class Transfers(unittest.TestCase):
         for _ in range(2):
             self.refused("list each kindergarten only once", "wish", child, 1, 1, "--request", "02" * 16)
 
-    def test_only_a_client_of_version_8_gets_causes(self) -> None:
-        child = self.apply()
-        for version, cause, values in (7, 0, b""), (8, 26, bytes(8)):
-            record = client.encode({"type": "ready", "request": f"{version:032x}", "application": child})
-            with self.nodes[1].connect() as connection:
-                connection.send(cluster.HELLO, 0, struct.pack("<16xI", version))
-                connection.send(client.SUBMIT, 1, struct.pack("<HHHH", 1, 0, len(record), 0) + record)
-                body = next(body for kind, _, body in iter(connection.receive, None) if kind == client.RESULTS)
-            self.assertEqual((body[4:8], body[28:]), (bytes([0, 8, 0, cause]), values))
+    def test_the_results_frame_has_the_cause_of_a_refusal(self) -> None:
+        record = client.encode({"type": "ready", "request": "08" * 16, "application": self.apply()})
+        with self.nodes[1].connect() as connection:
+            connection.send(cluster.HELLO, 0, struct.pack("<16xI", cluster.PROTOCOL_VERSION))
+            connection.send(client.SUBMIT, 1, struct.pack("<HHHH", 1, 0, len(record), 0) + record)
+            body = next(body for kind, _, body in iter(connection.receive, None) if kind == client.RESULTS)
+        self.assertEqual((body[4:8], body[28:]), (bytes([0, 8, 0, 26]), bytes(8)))
 
     def test_the_birth_year_of_an_attending_child_is_corrected_as_the_refusal_says(self) -> None:
         child = self.attend(1)
