@@ -234,9 +234,7 @@ class Directories(unittest.TestCase):
     def test_a_wrong_number_at_the_first_start_can_be_mended(self):
         """The guide's block was typed as it stands, on another machine than the first."""
         second = ["--id", "2", "--cluster", f"2=127.0.0.1:{self.node.peer}"]
-        with socket.socket() as taken:
-            taken.bind(("127.0.0.1", self.node.client))
-            taken.listen()
+        with socket.create_server(("127.0.0.1", self.node.client)):
             self.assertIn("is in use", self.refused())
         wrong = f"if 2 is right, delete {self.node.directory}/identity and start again"
         self.assertIn(wrong, self.refused(*second, code=3))
