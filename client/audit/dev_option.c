@@ -7,6 +7,27 @@
 
 #include <string.h>
 
+static bool uses_trial_key;
+
+static void advise_on_stopped_node(void)
+{
+    kz_report("a trial node's key is deleted when the node stops. To read the copy of an earlier "
+              "trial node without verifying it, omit --dev");
+}
+
+const struct kz_trial_directory *kz_audit_find_trial_node(void)
+{
+    const struct kz_trial_directory *trial = kz_cli_find_trial_node(0);
+    uses_trial_key = trial != NULL;
+    if (trial == NULL) advise_on_stopped_node();
+    return trial;
+}
+
+void kz_audit_advise_on_trial_node(int exit_code)
+{
+    if (uses_trial_key && exit_code == KZ_EXIT_NOT_VERIFIED) advise_on_stopped_node();
+}
+
 static bool names_cluster(const struct kz_audit_command *command, const char *option)
 {
     /* The --from of `fetch` is a portal, which a trial node does not have. */
@@ -36,7 +57,7 @@ bool kz_audit_use_trial_node(const struct kz_audit_command *command,
         if (parser->on_command_line[i] && names_cluster(command, name))
             return kz_cli_refuse_with_dev(name);
     }
-    const struct kz_trial_directory *trial = kz_cli_find_trial_node(0);
+    const struct kz_trial_directory *trial = kz_audit_find_trial_node();
     if (trial == NULL) return false;
 
     bool takes_cluster_file = set_default(parser, "--cluster-file", trial->cluster_file);

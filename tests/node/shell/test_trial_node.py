@@ -215,6 +215,22 @@ class TrialNode(unittest.TestCase):
             self.assertRegex(self.user.run(command, 2).stderr, advice)
         self.assertIn("usage:", self.user.run("kezek --dev help apply && kezek-audit --dev help verify").stdout)
 
+    def test_the_audit_says_how_to_read_the_copy_of_a_stopped_node(self) -> None:
+        self.user.run(self.user.start())
+        self.user.run("kezek --dev snapshot save copy")
+        self.user.node.terminate()
+        self.user.node.wait()
+        commands = "kezek-audit journal --data copy", "kezek-audit territory list --data copy"
+        for command in commands:
+            self.assertIn("omit --dev", self.user.run(f"{command} --dev", 2).stderr)
+        self.user.start()
+        for command in commands:
+            self.assertIn("omit --dev", self.user.run(f"{command} --dev", 7).stderr)
+            self.assertIn("Алматы", self.user.run(command).stdout)
+
+    def test_a_repeated_dev_is_not_taken_for_a_command(self) -> None:
+        self.assertIn("--dev is given twice", self.user.run("kezek-audit --dev --dev verify --data copy", 2).stderr)
+
     def test_dev_waits_for_a_node_that_is_starting(self) -> None:
         self.user.run(f"kezekd --dev & {CREATE} --dev --timeout {int(cluster.PATIENCE_S)}; code=$?; "
                       "kill $!; wait; exit $code")
