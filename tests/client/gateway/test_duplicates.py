@@ -205,7 +205,9 @@ class Races(unittest.TestCase):
                 self.town.write("details", "set", 1, self.town.directory / "closed.json")
                 link = crowded_town.Connection(second.port).send(wire.Request(APPLICATIONS, body, id=key).encode())
                 self.assertEqual(second.post(APPLICATIONS, body, key=used)[0], 422)
-            self.assertEqual(link.read().status, 503)
+                self.assertEqual(link.read().status, 503)
+                self.assertEqual(second.post(APPLICATIONS, body, key=key)[1]["type"], "busy")
+            second.catch_up()
             self.assertEqual(second.post(APPLICATIONS, body, key=key)[1]["type"], "territory_closed")
 
     def test_of_simultaneous_applications_only_one_reaches_the_ledger(self) -> None:
